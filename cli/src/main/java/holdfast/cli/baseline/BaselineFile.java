@@ -7,7 +7,6 @@ import holdfast.audit.baseline.BaselineWriter;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
-import holdfast.base.text.Digests;
 import holdfast.base.text.Reasons;
 import holdfast.base.yaml.TextFile;
 import holdfast.cli.console.OutputFile;
@@ -153,13 +152,14 @@ public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
     }
 
     boolean has(ApprovedFleet fleet) {
-        return content.filter(
-                        present -> present.equals(fleet) || digests(present).equals(digests(fleet)))
+        return content.filter(present -> present.equals(fleet) || haveSameText(present, fleet))
                 .isPresent();
     }
 
-    private static List<String> digests(ApprovedFleet fleet) {
-        return BaselineWriter.parts(fleet).map(Digests::sha256).toList();
+    private static boolean haveSameText(ApprovedFleet one, ApprovedFleet other) {
+        Iterator<String> ofOther = BaselineWriter.parts(other).iterator();
+        return BaselineWriter.parts(one).allMatch(part -> ofOther.hasNext() && part.equals(ofOther.next()))
+                && !ofOther.hasNext();
     }
 
     boolean isAt(Path other) {

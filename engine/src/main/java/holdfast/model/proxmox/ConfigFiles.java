@@ -175,6 +175,9 @@ public record ConfigFiles(
             unread.remove(member.node());
             unread.removeAll(member.ownGuests());
         }
-        return new ConfigSnapshot(items, unread);
+        // Most texts equal those of other nodes, or those of the baseline file, which is in memory at the same time.
+        SortedMap<String, String> sharing = new TreeMap<>();
+        items.forEach((item, text) -> sharing.put(item.intern(), text.intern()));
+        return new ConfigSnapshot(sharing, unread);
     }
 }
