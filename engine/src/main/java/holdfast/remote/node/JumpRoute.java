@@ -1,8 +1,6 @@
 package holdfast.remote.node;
 
-import holdfast.remote.node.ssh.config.SshDestination;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /**
@@ -21,7 +19,7 @@ public record JumpRoute(List<Hop> hops, String personal) {
     public record Hop(String host, int port, HostKey key) {
 
         private String address() {
-            return SshDestination.text(host, OptionalInt.of(port));
+            return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
         }
 
         private String keyLine() {
