@@ -15,6 +15,7 @@ import holdfast.operation.journal.JournalException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -116,6 +117,40 @@ final class HealthCheckTest extends OwnState {
             assertThat(failed.code()).as(failed.out()).isEqualTo(4);
             assertThat(failed.out().replaceAll("\\s+", " ")).contains("from pve2 to pve1", "root@192.0.2.12");
             assertThat(first.has(ROOT_LOGIN)).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void peerWhoseSessionHangsAfterTheChangeLeavesTimeToConfirmIt() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
+            SimulatedNode first = cluster.node(1);
+            AtomicBoolean hasHung = new AtomicBoolean();
+            cluster.node(2)
+                    .fault(new Fault.When(
+                            () -> first.has(ROOT_LOGIN) && !hasHung.getAndSet(true), new Fault.HangInCommand()));
+
+            Invocation fixed = fix(cluster, "--checks", "sshd.root-login", "--confirm-timeout=50");
+
+            assertThat(fixed.code()).as(fixed.out()).isZero();
+            assertThat(hasHung).isTrue();
+            assertThat(first.has(ROOT_LOGIN)).isTrue();
+        }
+    }
+
+    /** In a limited run, a host with a peer's name could belong to a clone of the cluster. */
+    @Test
+    @Tag("exhaustive")
+    void loginsAreTestedThroughTheMemberUnlessEveryPeerWasScanned() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
+            cluster.node(1).file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);
+
+            Invocation failed = fix(cluster, "--checks", "sshd.root-login", "-l", "pve1,pve2");
+
+            assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+            assertThat(failed.out().replaceAll("\\s+", " ")).contains("between pve1 and pve2");
         }
     }
 

@@ -134,6 +134,11 @@ final class Applier implements AutoCloseable {
         health.exclude(host);
     }
 
+    /** Takes a change that will not be tried, so that nothing is kept for its turn. */
+    void skipped(TargetPlan plan) {
+        health.skipped(plan);
+    }
+
     private ConfigChange.Kind kindOf(TargetPlan plan) {
         if (plan.isUndo()) {
             return ConfigChange.Kind.UNDO;

@@ -76,6 +76,11 @@ final class NodeHealth implements AutoCloseable {
         byLane.values().forEach(lane -> lane.exclude(host));
     }
 
+    /** Takes a change that will not be tried. */
+    void skipped(TargetPlan plan) {
+        peerSessions.ended(plan);
+    }
+
     private HealthTester tester(Target node, RootSession session, TargetPlan plan) {
         return new HealthTester(sessions, node, session, peerSessions.around(plan));
     }

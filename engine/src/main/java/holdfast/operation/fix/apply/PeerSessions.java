@@ -9,7 +9,6 @@ import holdfast.remote.node.Target;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,20 +48,15 @@ final class PeerSessions implements AutoCloseable {
     /** Takes the changes of the run. */
     PeerSessions(Logins logins, List<TargetPlan> changes) {
         this.logins = logins;
-        Set<ClusterId> cloned = new HashSet<>();
         for (TargetPlan change : changes) {
             if (change.guarded()
                     && change.stage() == Stage.NODE
                     && change.peers().authority().isPresent()) {
                 Members members = clusters.computeIfAbsent(ClusterId.of(change), _ -> new Members());
                 members.notTried.put(change.peers().name(), change.executor().target());
-                if (!members.waiting.add(change.peers().name())) {
-                    cloned.add(ClusterId.of(change));
-                }
+                members.waiting.add(change.peers().name());
             }
         }
-        // A clone has the CA and the names of its original, so a test could run on the wrong one.
-        clusters.keySet().removeAll(cloned);
     }
 
     private Optional<Members> membersOf(TargetPlan change) {
@@ -130,19 +124,14 @@ final class PeerSessions implements AutoCloseable {
         return open;
     }
 
-    /** Excludes a host whose login was not set up, and which therefore has no turn. */
+    /** Excludes a host whose login was not set up. */
     void exclude(String host) {
         for (Members members : clusters.values()) {
-            members.notTried.forEach((name, target) -> {
-                if (target.name().equals(host)) {
-                    members.notTried.remove(name);
-                    members.waiting.remove(name);
-                }
-            });
+            members.notTried.values().removeIf(target -> target.name().equals(host));
         }
     }
 
-    /** Ends a member's turn. */
+    /** Ends a member's turn, or records that it was skipped. */
     void ended(TargetPlan change) {
         membersOf(change).ifPresent(members -> {
             members.waiting.remove(change.peers().name());

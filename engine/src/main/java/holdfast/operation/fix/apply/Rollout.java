@@ -353,6 +353,9 @@ public final class Rollout {
                 current.remove(Thread.currentThread());
             }
         }
+        if (outcome.state() == State.NOT_TOUCHED) {
+            applier.skipped(target);
+        }
         if (outcome.state() != State.APPLIED
                 && (target.stage() == Stage.ACCOUNT || target.stage() == Stage.INVENTORY)) {
             withoutLogin.add(target.executor().target().name());

@@ -49,6 +49,9 @@ public record HealthTester(Sessions sessions, Target node, RootSession session, 
 
     private static final Duration LIMIT = Duration.ofSeconds(50);
 
+    /** Enough for a login that times out. A session on a peer that hangs must leave time to test through the node. */
+    private static final Duration LIMIT_ON_PEER = Duration.ofSeconds(18);
+
     private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout");
 
     /** An sshd does this for a moment because of MaxStartups, or always because of hosts.deny or pam_access. */
@@ -136,7 +139,7 @@ public record HealthTester(Sessions sessions, Target node, RootSession session, 
         List<HealthItem> fromThere =
                 logins.stream().map(item -> item.onPeer().orElseThrow().item()).toList();
         try {
-            return Optional.of(failures(logins, run(onPeer, script(fromThere))));
+            return Optional.of(failures(logins, run(onPeer, script(fromThere), LIMIT_ON_PEER)));
         } catch (NodeException _) {
             // The next test fails at once, instead of waiting for this session again.
             onPeer.close();
@@ -175,11 +178,11 @@ public record HealthTester(Sessions sessions, Target node, RootSession session, 
     }
 
     private String run(String calls) throws NodeException {
-        return run(session, calls);
+        return run(session, calls, LIMIT);
     }
 
-    private static String run(RootSession session, String calls) throws NodeException {
-        RootSession.ScriptResult result = session.query(FUNCTIONS + calls, LIMIT, NodeScript.OUTPUT_LIMIT);
+    private static String run(RootSession session, String calls, Duration limit) throws NodeException {
+        RootSession.ScriptResult result = session.query(FUNCTIONS + calls, limit, NodeScript.OUTPUT_LIMIT);
         if (!result.ok()) {
             throw new NodeException(
                     Phase.PROBE,

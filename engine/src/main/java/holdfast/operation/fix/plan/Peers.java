@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param name the node's name in the cluster
  * @param address the address at which members reach it; empty if unknown
  * @param others the other online members, in ring order starting after this node
- * @param authority the key of the cluster's CA, which distinguishes clusters with the same names; empty if it was not read
+ * @param authority the key of the cluster's CA, which distinguishes clusters with the same names; empty if it was not read,
+ *     or if the run cannot be sure which of its hosts the other members are
  */
 public record Peers(String name, Optional<String> address, List<Peer> others, Optional<String> authority) {
 

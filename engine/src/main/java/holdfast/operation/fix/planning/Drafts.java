@@ -15,6 +15,7 @@ import holdfast.model.policy.Policy;
 import holdfast.operation.fix.guard.AdminHandover;
 import holdfast.operation.fix.guard.Lockouts.Objection;
 import holdfast.operation.fix.login.Logins;
+import holdfast.operation.fix.plan.Peers;
 import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.fix.plan.PlanException.RefusalReason;
 import holdfast.operation.fix.plan.Refusal;
@@ -64,6 +65,7 @@ public final class Drafts {
             Optional<String> account,
             Optional<String> cluster,
             Scan.Seen executor,
+            Peers peers,
             List<Scan.Seen> verifiedOn,
             List<Proposal> proposals) {
 
@@ -86,7 +88,7 @@ public final class Drafts {
                         .reduce(RefusalReason::and)
                         .ifPresentOrElse(reason -> refusals.add(refusal(proposal, reason)), () -> kept.add(proposal));
             }
-            return new Draft(target, account, cluster, executor, verifiedOn, kept);
+            return new Draft(target, account, cluster, executor, peers, verifiedOn, kept);
         }
     }
 
@@ -146,6 +148,8 @@ public final class Drafts {
         List<Draft> drafts = new ArrayList<>();
         ofNodes.forEach((name, proposals) -> {
             Scan.Seen seen = proposals.get(0).seen();
+            Peers peers = ScannedPeers.of(
+                    seen, clusterOf.containsKey(name) ? members(clusterOf.get(name), seenOf) : List.of(seen));
             proposals.stream()
                     .collect(Collectors.groupingBy(
                             proposal -> account(proposal, lacksAdminKey), LinkedHashMap::new, Collectors.toList()))
@@ -155,6 +159,7 @@ public final class Drafts {
                             account,
                             Optional.empty(),
                             seen,
+                            peers,
                             List.of(seen),
                             own)));
         });
@@ -240,13 +245,20 @@ public final class Drafts {
 
     private static Draft draft(
             String target, ClusterResult cluster, List<Proposal> proposals, Map<String, Scan.Seen> seenOf) {
+        Scan.Seen executor = proposals.get(0).seen();
+        List<Scan.Seen> members = members(cluster, seenOf);
         return new Draft(
                 target,
                 Optional.empty(),
                 Optional.of(cluster.name()),
-                proposals.get(0).seen(),
-                cluster.members().stream().map(seenOf::get).toList(),
+                executor,
+                ScannedPeers.of(executor, members),
+                members,
                 proposals);
+    }
+
+    private static List<Scan.Seen> members(ClusterResult cluster, Map<String, Scan.Seen> seenOf) {
+        return cluster.members().stream().map(seenOf::get).toList();
     }
 
     /** Refuses a cluster-wide change that would harm a member or cannot be evaluated on one. */

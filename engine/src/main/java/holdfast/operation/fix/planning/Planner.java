@@ -27,7 +27,6 @@ import holdfast.operation.fix.login.Logins;
 import holdfast.operation.fix.node.RemoteFiles;
 import holdfast.operation.fix.node.RemoteFiles.RemoteFile;
 import holdfast.operation.fix.plan.AccessSummary;
-import holdfast.operation.fix.plan.Peers;
 import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.fix.plan.PlanException;
 import holdfast.operation.fix.plan.PlanException.RefusalReason;
@@ -364,11 +363,7 @@ public final class Planner {
                         : Optional.empty(),
                 draft.executor().assignment(),
                 draft.verifiedOn().stream().map(Scan.Seen::assignment).toList(),
-                draft.executor()
-                        .membership()
-                        .map(Peers::of)
-                        .orElse(Peers.NONE)
-                        .withAuthority(draft.executor().authority()),
+                draft.peers(),
                 proposals.stream().anyMatch(proposal -> proposal.steps().risk() == FixRisk.GUARDED),
                 proposals.stream()
                         .filter(proposal -> !proposal.partial())
