@@ -2,7 +2,6 @@ package holdfast.model.access;
 
 import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Pool;
-import holdfast.model.access.UserConfig.Role;
 import holdfast.model.access.UserConfig.Token;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -40,6 +39,8 @@ public final class Permissions {
     private final Map<String, List<Pool>> poolsOf = new HashMap<>();
     private final Map<Principal, List<Grant>> bySubject = new HashMap<>();
     private final NavigableMap<String, Pool> poolByPath = new TreeMap<>();
+    private final Map<String, SortedMap<String, Boolean>> propagatingByRole = new HashMap<>();
+    private final Map<String, SortedMap<String, Boolean>> localByRole = new HashMap<>();
 
     private final SortedSet<String> listed = new TreeSet<>();
     private @Nullable PathIndex listedIndex;
@@ -120,8 +121,9 @@ public final class Permissions {
      */
     public record EffectivePermissions(SortedMap<String, HeldRole> roles, SortedMap<String, Boolean> privileges) {
         public EffectivePermissions {
-            roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
-            privileges = Collections.unmodifiableSortedMap(new TreeMap<>(privileges));
+            // A scan makes millions of lookups, so the maps are not copied. Their creator never changes them again.
+            roles = Collections.unmodifiableSortedMap(roles);
+            privileges = Collections.unmodifiableSortedMap(privileges);
         }
 
         public boolean has(String privilege) {
@@ -155,7 +157,8 @@ public final class Permissions {
             EffectivePermissions own = computed(subject, path);
             return token.user().equals(UserConfig.ROOT) ? own : intersection(own, owner);
         }
-        return subject.equals(Principal.user(UserConfig.ROOT)) ? allPrivileges() : computed(subject, path);
+        boolean isRoot = subject.kind() == Principal.Kind.USER && subject.id().equals(UserConfig.ROOT);
+        return isRoot ? allPrivileges() : computed(subject, path);
     }
 
     /** Counts work that is as expensive as this many lookups against the limit. */
@@ -278,15 +281,26 @@ public final class Permissions {
     }
 
     private EffectivePermissions effective(SortedMap<String, HeldRole> roles) {
+        if (roles.size() == 1) {
+            return new EffectivePermissions(
+                    roles, privilegesOf(roles.firstEntry().getValue()));
+        }
         SortedMap<String, Boolean> privileges = new TreeMap<>();
-        roles.values().forEach(held -> {
-            Role role = config.roles().get(held.role());
-            if (role != null) {
-                role.privileges()
-                        .forEach(privilege -> privileges.merge(privilege, held.propagate(), Boolean::logicalOr));
-            }
-        });
+        for (HeldRole held : roles.values()) {
+            privilegesOf(held)
+                    .forEach((privilege, propagate) -> privileges.merge(privilege, propagate, Boolean::logicalOr));
+        }
         return new EffectivePermissions(roles, privileges);
+    }
+
+    private SortedMap<String, Boolean> privilegesOf(HeldRole held) {
+        return (held.propagate() ? propagatingByRole : localByRole).computeIfAbsent(held.role(), name -> {
+            SortedMap<String, Boolean> privileges = new TreeMap<>();
+            config.role(name)
+                    .ifPresent(role ->
+                            role.privileges().forEach(privilege -> privileges.put(privilege, held.propagate())));
+            return privileges;
+        });
     }
 
     /** The roles from the path's own entries or inherited from above, without pools. */
