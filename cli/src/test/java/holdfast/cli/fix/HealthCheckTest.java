@@ -142,7 +142,7 @@ final class HealthCheckTest extends OwnState {
     /** In a limited run, a host with a peer's name could belong to a clone of the cluster. */
     @Test
     @Tag("exhaustive")
-    void loginsAreTestedThroughTheMemberUnlessEveryPeerWasScanned() throws IOException {
+    void loginsOfALimitedRunAreTestedThroughTheMember() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             permitRootLoginEverywhere(cluster);
             cluster.node(1).file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);

@@ -247,7 +247,8 @@ public record FixWorkflow(
                         request.ignoreQuorum(),
                         guard,
                         breakGlassCheck)
-                .overwriting(new ManualEdits.Overwriting(request.overwritten(), request.reconciles()));
+                .overwriting(new ManualEdits.Overwriting(request.overwritten(), request.reconciles()))
+                .limited(!request.unselected().isEmpty());
         Scan.Result findings = blocked.withheld(permitted.findings());
         return blocked.appliedTo(planner.plan(findings, logins, permitted.endedAccess()));
     }

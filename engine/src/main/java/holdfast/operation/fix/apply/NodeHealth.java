@@ -53,7 +53,7 @@ final class NodeHealth implements AutoCloseable {
     private final Logins logins;
     private final PeerSessions peerSessions;
 
-    private final Map<String, ReadAhead> byLane = new HashMap<>();
+    private final Map<LaneAndAuthority, ReadAhead> byCluster = new HashMap<>();
 
     /** Takes the changes of the run. */
     NodeHealth(Sessions sessions, Logins logins, List<TargetPlan> changes) {
@@ -61,8 +61,8 @@ final class NodeHealth implements AutoCloseable {
         this.logins = logins;
         this.peerSessions = new PeerSessions(logins, changes);
         changes.stream()
-                .collect(Collectors.groupingBy(TargetPlan::lane))
-                .forEach((lane, ofLane) -> byLane.put(lane, new ReadAhead(sessions, logins, ofLane)));
+                .collect(Collectors.groupingBy(LaneAndAuthority::of))
+                .forEach((cluster, own) -> byCluster.put(cluster, new ReadAhead(sessions, logins, own)));
     }
 
     @Override
@@ -73,7 +73,7 @@ final class NodeHealth implements AutoCloseable {
     /** Takes a host that the run must no longer log in to. */
     void exclude(String host) {
         peerSessions.exclude(host);
-        byLane.values().forEach(lane -> lane.exclude(host));
+        byCluster.values().forEach(cluster -> cluster.exclude(host));
     }
 
     /** Takes a change that will not be tried. */
@@ -86,7 +86,7 @@ final class NodeHealth implements AutoCloseable {
     }
 
     private ReadAhead readAhead(TargetPlan plan) {
-        return Objects.requireNonNull(byLane.get(plan.lane()));
+        return Objects.requireNonNull(byCluster.get(LaneAndAuthority.of(plan)));
     }
 
     /** Takes the members that the quorum check has just logged in to, so that the health check need not. */

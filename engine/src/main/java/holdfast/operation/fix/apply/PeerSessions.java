@@ -27,13 +27,6 @@ final class PeerSessions implements AutoCloseable {
     /** The batches of a large fleet can leave many clusters half changed. */
     private static final int MAX_SESSIONS = 64;
 
-    /** Two clusters can have the same name, and members with the same names and addresses. */
-    private record ClusterId(String lane, Optional<String> authority) {
-        static ClusterId of(TargetPlan change) {
-            return new ClusterId(change.lane(), change.peers().authority());
-        }
-    }
-
     /** The members of one cluster, by their names in it. Their turns never overlap. */
     private static final class Members {
         final Map<String, Target> notTried = new ConcurrentHashMap<>();
@@ -42,7 +35,7 @@ final class PeerSessions implements AutoCloseable {
     }
 
     private final Logins logins;
-    private final Map<ClusterId, Members> clusters = new HashMap<>();
+    private final Map<LaneAndAuthority, Members> clusters = new HashMap<>();
     private final Semaphore places = new Semaphore(MAX_SESSIONS);
 
     /** Takes the changes of the run. */
@@ -51,8 +44,8 @@ final class PeerSessions implements AutoCloseable {
         for (TargetPlan change : changes) {
             if (change.guarded()
                     && change.stage() == Stage.NODE
-                    && change.peers().authority().isPresent()) {
-                Members members = clusters.computeIfAbsent(ClusterId.of(change), _ -> new Members());
+                    && change.peers().areKnownHosts()) {
+                Members members = clusters.computeIfAbsent(LaneAndAuthority.of(change), _ -> new Members());
                 members.notTried.put(change.peers().name(), change.executor().target());
                 members.waiting.add(change.peers().name());
             }
@@ -60,7 +53,7 @@ final class PeerSessions implements AutoCloseable {
     }
 
     private Optional<Members> membersOf(TargetPlan change) {
-        return Optional.ofNullable(clusters.get(ClusterId.of(change))).filter(_ -> change.stage() == Stage.NODE);
+        return Optional.ofNullable(clusters.get(LaneAndAuthority.of(change))).filter(_ -> change.stage() == Stage.NODE);
     }
 
     /**

@@ -82,8 +82,6 @@ final class ReadAhead {
         }
         List<TargetPlan> group = unread.subList(unread.indexOf(current), unread.size()).stream()
                 .filter(change -> change.stage() == current.stage())
-                .filter(change ->
-                        change.peers().authority().equals(current.peers().authority()))
                 .filter(change -> !excluded.contains(change.executor().target().name()))
                 .limit(MEMBERS)
                 .toList();

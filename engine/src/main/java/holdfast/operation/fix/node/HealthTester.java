@@ -49,8 +49,8 @@ public record HealthTester(Sessions sessions, Target node, RootSession session, 
 
     private static final Duration LIMIT = Duration.ofSeconds(50);
 
-    /** Enough for a login that times out. A session on a peer that hangs must leave time to test through the node. */
-    private static final Duration LIMIT_ON_PEER = Duration.ofSeconds(18);
+    /** A little more than {@code peer_ssh} allows. A session on a peer that hangs must leave time to test through the node. */
+    private static final Duration LOGIN_LIMIT = Duration.ofSeconds(17);
 
     private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout");
 
@@ -138,8 +138,11 @@ public record HealthTester(Sessions sessions, Target node, RootSession session, 
         RootSession onPeer = Objects.requireNonNull(onPeers.get(peer));
         List<HealthItem> fromThere =
                 logins.stream().map(item -> item.onPeer().orElseThrow().item()).toList();
+        // A test through a network logs in twice.
+        int loginsInSequence = fromThere.stream().anyMatch(item -> item.method() == HealthItem.Method.NETWORK) ? 2 : 1;
         try {
-            return Optional.of(failures(logins, run(onPeer, script(fromThere), LIMIT_ON_PEER)));
+            return Optional.of(
+                    failures(logins, run(onPeer, script(fromThere), LOGIN_LIMIT.multipliedBy(loginsInSequence))));
         } catch (NodeException _) {
             // The next test fails at once, instead of waiting for this session again.
             onPeer.close();

@@ -19,10 +19,11 @@ import java.util.Optional;
  * @param name the node's name in the cluster
  * @param address the address at which members reach it; empty if unknown
  * @param others the other online members, in ring order starting after this node
- * @param authority the key of the cluster's CA, which distinguishes clusters with the same names; empty if it was not read,
- *     or if the run cannot be sure which of its hosts the other members are
+ * @param authority the key of the cluster's CA, which distinguishes clusters with the same names; empty if it was not read
+ * @param areKnownHosts whether the run's hosts with this CA and the names of the others are certain to be those members
  */
-public record Peers(String name, Optional<String> address, List<Peer> others, Optional<String> authority) {
+public record Peers(
+        String name, Optional<String> address, List<Peer> others, Optional<String> authority, boolean areKnownHosts) {
 
     /** Another member and its address. */
     public record Peer(String name, String address) {}
@@ -38,11 +39,11 @@ public record Peers(String name, Optional<String> address, List<Peer> others, Op
     }
 
     public Peers(String name, Optional<String> address, List<Peer> others) {
-        this(name, address, others, Optional.empty());
+        this(name, address, others, Optional.empty(), /* areKnownHosts= */ false);
     }
 
-    public Peers withAuthority(Optional<CaIdentity> ca) {
-        return new Peers(name, address, others, ca.map(CaIdentity::key));
+    public Peers identifiedBy(Optional<CaIdentity> ca, boolean areKnown) {
+        return new Peers(name, address, others, ca.map(CaIdentity::key), areKnown && ca.isPresent());
     }
 
     public static Peers of(Membership membership) {

@@ -15,7 +15,6 @@ import holdfast.model.policy.Policy;
 import holdfast.operation.fix.guard.AdminHandover;
 import holdfast.operation.fix.guard.Lockouts.Objection;
 import holdfast.operation.fix.login.Logins;
-import holdfast.operation.fix.plan.Peers;
 import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.fix.plan.PlanException.RefusalReason;
 import holdfast.operation.fix.plan.Refusal;
@@ -65,7 +64,7 @@ public final class Drafts {
             Optional<String> account,
             Optional<String> cluster,
             Scan.Seen executor,
-            Peers peers,
+            boolean hasKnownPeers,
             List<Scan.Seen> verifiedOn,
             List<Proposal> proposals) {
 
@@ -88,18 +87,23 @@ public final class Drafts {
                         .reduce(RefusalReason::and)
                         .ifPresentOrElse(reason -> refusals.add(refusal(proposal, reason)), () -> kept.add(proposal));
             }
-            return new Draft(target, account, cluster, executor, peers, verifiedOn, kept);
+            return new Draft(target, account, cluster, executor, hasKnownPeers, verifiedOn, kept);
         }
     }
 
     /**
      * Groups the remedies of a scan into drafts.
      *
+     * @param withKnownPeers see {@link ScannedPeers}
      * @param lacksAdminKey see {@code OperatorGuard.lacksAdminKey}
      * @param refusals receives the proposals that are refused
      */
     static List<Draft> of(
-            Scan.Result scanned, List<Check<?>> checks, Predicate<Assignment> lacksAdminKey, List<Refusal> refusals) {
+            Scan.Result scanned,
+            List<Check<?>> checks,
+            Set<String> withKnownPeers,
+            Predicate<Assignment> lacksAdminKey,
+            List<Refusal> refusals) {
         Map<String, ClusterResult> clusterOf = new HashMap<>();
         scanned.clusters().forEach(cluster -> cluster.members().forEach(member -> clusterOf.put(member, cluster)));
         Map<String, List<Proposal>> ofNodes = new LinkedHashMap<>();
@@ -148,8 +152,6 @@ public final class Drafts {
         List<Draft> drafts = new ArrayList<>();
         ofNodes.forEach((name, proposals) -> {
             Scan.Seen seen = proposals.get(0).seen();
-            Peers peers = ScannedPeers.of(
-                    seen, clusterOf.containsKey(name) ? members(clusterOf.get(name), seenOf) : List.of(seen));
             proposals.stream()
                     .collect(Collectors.groupingBy(
                             proposal -> account(proposal, lacksAdminKey), LinkedHashMap::new, Collectors.toList()))
@@ -159,7 +161,7 @@ public final class Drafts {
                             account,
                             Optional.empty(),
                             seen,
-                            peers,
+                            withKnownPeers.contains(name),
                             List.of(seen),
                             own)));
         });
@@ -245,20 +247,14 @@ public final class Drafts {
 
     private static Draft draft(
             String target, ClusterResult cluster, List<Proposal> proposals, Map<String, Scan.Seen> seenOf) {
-        Scan.Seen executor = proposals.get(0).seen();
-        List<Scan.Seen> members = members(cluster, seenOf);
         return new Draft(
                 target,
                 Optional.empty(),
                 Optional.of(cluster.name()),
-                executor,
-                ScannedPeers.of(executor, members),
-                members,
+                proposals.get(0).seen(),
+                /* hasKnownPeers= */ false,
+                cluster.members().stream().map(seenOf::get).toList(),
                 proposals);
-    }
-
-    private static List<Scan.Seen> members(ClusterResult cluster, Map<String, Scan.Seen> seenOf) {
-        return cluster.members().stream().map(seenOf::get).toList();
     }
 
     /** Refuses a cluster-wide change that would harm a member or cannot be evaluated on one. */

@@ -27,6 +27,7 @@ import holdfast.operation.fix.login.Logins;
 import holdfast.operation.fix.node.RemoteFiles;
 import holdfast.operation.fix.node.RemoteFiles.RemoteFile;
 import holdfast.operation.fix.plan.AccessSummary;
+import holdfast.operation.fix.plan.Peers;
 import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.fix.plan.PlanException;
 import holdfast.operation.fix.plan.PlanException.RefusalReason;
@@ -82,6 +83,7 @@ public final class Planner {
     private final OperatorGuard operatorGuard;
     private final Check.OfNode<?> breakGlassCheck;
     private ManualEdits.Overwriting overwriting = new ManualEdits.Overwriting(Set.of(), false);
+    private boolean isLimited;
 
     /**
      * Creates a planner.
@@ -115,6 +117,12 @@ public final class Planner {
         return this;
     }
 
+    /** Says whether the scan leaves out hosts of the inventory, so that it could have mixed two clones of a cluster. */
+    public Planner limited(boolean leavesOutHosts) {
+        isLimited = leavesOutHosts;
+        return this;
+    }
+
     /**
      * Plans the fixes for a scan.
      *
@@ -124,7 +132,9 @@ public final class Planner {
     public Plan plan(Scan.Result scanned, InventoryLogins inventory, List<Refusal> withheld)
             throws InterruptedException {
         List<Refusal> refusals = new ArrayList<>(withheld);
-        List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, operatorGuard::lacksAdminKey, refusals);
+        Scan.Result merged = AliasMerger.of(scanned);
+        Set<String> withKnownPeers = isLimited ? Set.of() : ScannedPeers.hostsWithKnownPeers(merged);
+        List<Draft> drafts = Drafts.of(merged, checks, withKnownPeers, operatorGuard::lacksAdminKey, refusals);
         // Only all targets together show whether the operator keeps a login. Each round refuses at least one fix.
         while (true) {
             List<Refusal> ofRound = new ArrayList<>(refusals);
@@ -363,7 +373,11 @@ public final class Planner {
                         : Optional.empty(),
                 draft.executor().assignment(),
                 draft.verifiedOn().stream().map(Scan.Seen::assignment).toList(),
-                draft.peers(),
+                draft.executor()
+                        .membership()
+                        .map(Peers::of)
+                        .orElse(Peers.NONE)
+                        .identifiedBy(draft.executor().authority(), draft.hasKnownPeers()),
                 proposals.stream().anyMatch(proposal -> proposal.steps().risk() == FixRisk.GUARDED),
                 proposals.stream()
                         .filter(proposal -> !proposal.partial())

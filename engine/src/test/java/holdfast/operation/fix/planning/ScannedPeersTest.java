@@ -22,24 +22,23 @@ final class ScannedPeersTest {
 
     @Test
     void membersThatWereEachScannedOnceAreKnown() {
-        assertThat(ScannedPeers.isOneHostEach(FIRST, List.of(FIRST, SECOND, THIRD)))
-                .isTrue();
+        assertThat(ScannedPeers.isOneHostEach(List.of(FIRST, SECOND, THIRD))).isTrue();
     }
 
     @Test
     void oneScannedMemberOfACloneMakesAllPeersAmbiguous() {
-        assertThat(ScannedPeers.isOneHostEach(FIRST, List.of(FIRST, SECOND, THIRD, THIRD)))
+        assertThat(ScannedPeers.isOneHostEach(List.of(FIRST, SECOND, THIRD, THIRD)))
                 .isFalse();
     }
 
     @Test
     void memberOfARenumberedCloneIsNotThePeerWithItsName() {
-        assertThat(ScannedPeers.isOneHostEach(FIRST, List.of(FIRST, SECOND, member("pve3", "10.9.0.3"))))
+        assertThat(ScannedPeers.isOneHostEach(List.of(FIRST, SECOND, member("pve3", "10.9.0.3"))))
                 .isFalse();
     }
 
     @Test
-    void limitedScanCouldHaveSelectedMembersOfTwoClones() {
-        assertThat(ScannedPeers.isOneHostEach(FIRST, List.of(FIRST, SECOND))).isFalse();
+    void peerThatWasNotReadLeavesRoomForAClone() {
+        assertThat(ScannedPeers.isOneHostEach(List.of(FIRST, SECOND))).isFalse();
     }
 }
