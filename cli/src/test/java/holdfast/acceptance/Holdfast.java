@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
+import holdfast.cli.ProgramCopy;
 import holdfast.lab.container.ExecOutcome;
 import holdfast.testkit.Await;
 import java.io.IOException;
@@ -198,20 +199,10 @@ public final class Holdfast implements AutoCloseable {
         return new Running(started.getLast(), name);
     }
 
-    /** Maven runs the tests before it builds the JAR, so the scenarios on container nodes use the classes. */
+    /** Maven runs the tests before it builds the JAR, so the scenarios on container nodes use a copy of the classes. */
     static List<String> program() {
         String launcher = System.getProperty(LAUNCHER_PROPERTY);
-        if (launcher != null) {
-            return List.of(launcher);
-        }
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "holdfast.cli.Main");
+        return launcher == null ? ProgramCopy.get().command() : List.of(launcher);
     }
 
     /** A command that was started. */

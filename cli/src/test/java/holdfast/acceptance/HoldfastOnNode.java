@@ -3,9 +3,9 @@ package holdfast.acceptance;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.base.text.Shell;
+import holdfast.cli.ProgramCopy;
 import holdfast.lab.container.ExecOutcome;
 import holdfast.testkit.Await;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,41 +46,39 @@ public final class HoldfastOnNode implements AutoCloseable {
 
     private void install() {
         String javaHome = System.getProperty("java.home");
-        List<String> classPath = classPath();
+        ProgramCopy program = program();
         List<String> tar = new ArrayList<>(List.of("tar", "-chPf", "-", "--ignore-failed-read", "--exclude=src.zip"));
         for (String part : List.of("bin/java", "conf", "lib", "release")) {
             tar.add(javaHome + "/" + part);
         }
-        tar.addAll(classPath);
+        program.jars().forEach(jar -> tar.add(jar.toString()));
+        tar.add(program.cache().toString());
         String extract = "umask 022; mkdir -p %1$s/project && tar -x --no-same-owner --no-same-permissions -C %1$s"
                 .formatted(DIRECTORY);
         workspace.run("sh", "-c", quoted(tar) + " | " + quoted(ssh("root", withKey(), extract)));
 
         String java = Shell.quote(DIRECTORY + javaHome + "/bin/java");
         assumeTrue(node.succeeds(java + " -version"), "this machine's Java does not run on the nodes");
-        String copies = classPath.stream().map(entry -> DIRECTORY + entry).collect(Collectors.joining(":"));
+        List<String> command = program.commandBelow(DIRECTORY, "-Dholdfast.stdin.terminal=true");
         String launcher = """
                 #!/bin/sh
                 cd %1$s/project || exit
                 export XDG_STATE_HOME="${XDG_STATE_HOME:-%1$s/state}" XDG_CONFIG_HOME=%1$s/config
-                exec %2$s -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \\
-                    -Dholdfast.program="$0" -Dholdfast.launcher="$0" -Dholdfast.stdin.terminal=true -cp %3$s holdfast.cli.Main "$@"
-                """.formatted(DIRECTORY, java, Shell.quote(copies));
+                exec %2$s -Dholdfast.program="$0" -Dholdfast.launcher="$0" %3$s "$@"
+                """.formatted(DIRECTORY, java, quoted(command.subList(1, command.size())));
         node.write(PROGRAM, launcher);
         node.sh("chmod 755 " + PROGRAM);
     }
 
-    /** Maven runs the tests before it builds the JAR, so the scenarios on container nodes use the classes. */
-    private static List<String> classPath() {
+    /** Maven runs the tests before it builds the JAR, so the scenarios on container nodes use a copy of the classes. */
+    private static ProgramCopy program() {
         String launcher = System.getProperty(Holdfast.LAUNCHER_PROPERTY);
-        if (launcher != null) {
-            return List.of(
-                    Path.of(launcher).resolveSibling("cli/target/holdfast.jar").toString());
+        if (launcher == null) {
+            return ProgramCopy.get();
         }
-        String all = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        return List.of(all.split(File.pathSeparator)).stream()
-                .filter(entry -> Files.exists(Path.of(entry)) && !entry.matches(".*(/test-classes|-tests\\.jar)"))
-                .toList();
+        // Java starts without a cache if the file is missing.
+        Path jar = Path.of(launcher).resolveSibling("cli/target/holdfast.jar");
+        return new ProgramCopy(List.of(jar), jar.resolveSibling("no-cache"));
     }
 
     private static String quoted(List<String> words) {

@@ -30,20 +30,9 @@ public record Launched(int code, String output) {
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(wrapper);
         command.addAll(OrdinaryUser.prefix());
-        command.addAll(List.of(
-                "/bin/sh",
-                "-c",
-                before + "exec \"$@\"",
-                "sh",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:-UsePerfData",
-                "-Dholdfast.program=./holdfast",
-                "-Dholdfast.state=" + directory.resolve("state"),
-                "-cp",
-                OrdinaryUser.classPath(),
-                "holdfast.cli.Main"));
+        command.addAll(List.of("/bin/sh", "-c", before + "exec \"$@\"", "sh"));
+        command.addAll(ProgramCopy.get()
+                .command("-Dholdfast.program=./holdfast", "-Dholdfast.state=" + directory.resolve("state")));
         command.addAll(List.of(words));
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);

@@ -1,18 +1,14 @@
 package holdfast.cli;
 
 import holdfast.lab.embedded.SimulatedCluster;
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * When the tests run as root, the program is started as the user {@code nobody}, because root bypasses permission
@@ -22,52 +18,12 @@ public final class OrdinaryUser {
 
     private static final int NOBODY = 65_534;
     private static final boolean ROOT = System.getProperty("user.name").equals("root");
-    private static final String CLASS_PATH =
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-
-    private static @Nullable String copiedClassPath;
 
     private OrdinaryUser() {}
 
     /** The command prefix that drops root privileges. */
     static List<String> prefix() {
         return ROOT ? List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups") : List.of();
-    }
-
-    /** The class path, copied to a location that the user can read. */
-    static synchronized String classPath() throws IOException, InterruptedException {
-        if (!ROOT) {
-            return CLASS_PATH;
-        }
-        if (copiedClassPath == null) {
-            Path copies = Files.createTempDirectory("holdfast-class-path");
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> remove(copies)));
-            List<String> command = new ArrayList<>(List.of(
-                    "sh",
-                    "-ec",
-                    "n=0; for entry; do cp -rL \"$entry\" \"$0/$n\"; n=$((n + 1)); done; chmod -R a+rX \"$0\"",
-                    copies.toString()));
-            List<String> entries = new ArrayList<>();
-            for (String entry : CLASS_PATH.split(File.pathSeparator)) {
-                if (!entry.isEmpty() && Files.exists(Path.of(entry))) {
-                    command.add(entry);
-                    entries.add(copies.resolve(Integer.toString(entries.size())).toString());
-                }
-            }
-            if (new ProcessBuilder(command).start().waitFor() != 0) {
-                throw new IOException("the class path could not be copied to " + copies);
-            }
-            copiedClassPath = String.join(File.pathSeparator, entries);
-        }
-        return copiedClassPath;
-    }
-
-    private static void remove(Path directory) {
-        try (Stream<Path> all = Files.walk(directory)) {
-            all.toList().reversed().forEach(path -> path.toFile().delete());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**

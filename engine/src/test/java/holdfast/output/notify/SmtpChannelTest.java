@@ -145,7 +145,7 @@ final class SmtpChannelTest {
     @ParameterizedTest
     @CsvSource({"127.0.0.1, does not offer a login", "127.0.0.2, certificate is for another host name"})
     void passwordNeedsTheRightHostAndALogin(String address, String error, @TempDir Path directory) throws Exception {
-        SSLContext tls = context(ChannelsTest.keys(directory.resolve("server.p12"), "RSA"));
+        SSLContext tls = context(ChannelsTest.keys(directory.resolve("server.p12"), "EC"));
         try (ServerSocket socket =
                 tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getByName(address))) {
             Thread.ofVirtual().start(() -> acceptOneMail(socket));
@@ -204,7 +204,7 @@ final class SmtpChannelTest {
         static void start() throws Exception {
             // Exim accesses this directory as its own user.
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-            Path keys = ChannelsTest.keys(directory.resolve("server.p12"), "RSA");
+            Path keys = ChannelsTest.keys(directory.resolve("server.p12"), "EC");
             exim = new Exim(Files.createDirectories(directory.resolve("exim")), keys);
             trust = Optional.of(TlsTrust.with(directory.resolve("exim/cert.pem")));
         }
