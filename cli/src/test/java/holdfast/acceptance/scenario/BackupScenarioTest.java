@@ -113,8 +113,7 @@ final class BackupScenarioTest extends Scenario {
     private void reconcileInAPipeline(Node node, String policy) {
         Pipeline pipeline = new Pipeline(cluster, client, holdfast.files());
         pipeline.commit("hosts", "%s ansible_host=%s ansible_user=root\n".formatted(node.name(), node.address()));
-        pipeline.commit(
-                "holdfast.yml", "inventory: hosts\npolicy: policy.yml\nbaseline: baseline.yml\ntime_factor: 5\n");
+        pipeline.commit("holdfast.yml", "inventory: hosts\npolicy: policy.yml\ntime_factor: 5\n");
         pipeline.commit("policy.yml", policy.formatted(60, KEY));
         pipeline.commit("policy.yml", "backup: { to: %s, recipients: [%s] }".formatted(SHARE, KEY));
         Map<String, String> options = Map.of("FIX_OPTIONS", "--overwrite=" + SCRIPT);
