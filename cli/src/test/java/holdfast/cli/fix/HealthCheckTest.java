@@ -8,13 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
+import holdfast.cli.Program;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import holdfast.operation.journal.JournalException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +141,49 @@ final class HealthCheckTest extends OwnState {
             assertThat(fixed.code()).as(fixed.out()).isZero();
             assertThat(hasHung).isTrue();
             assertThat(first.has(ROOT_LOGIN)).isTrue();
+        }
+    }
+
+    /** sshd and fail2ban would count the refused login. */
+    @Test
+    @Tag("exhaustive")
+    void peerWhoseAccountFailedGetsNoLoginForTheOthersTests() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
+            Path policy = Files.writeString(
+                    directory.resolve("policy.yml"),
+                    "host: { admin_user: admin, admin_keys: ['%s'] }".formatted(AdminAccountFixTest.loginKey(cluster)));
+            SimulatedNode first = cluster.node(1);
+            List<Boolean> loginsDuringTurn = new CopyOnWriteArrayList<>();
+            cluster.node(3).file("/state/refuse-admin", "").refuseLoginsWhile(() -> {
+                boolean isSwitched = inventoryUsesAdmin(cluster);
+                loginsDuringTurn.add(isSwitched && !first.has(ROOT_LOGIN));
+                return false;
+            });
+
+            Invocation fixed = Program.of(cluster)
+                    .run(
+                            "fix",
+                            "--yes",
+                            "--inventory=" + cluster.inventory(),
+                            "-F",
+                            cluster.sshConfig().toString(),
+                            "--checks=host.admin-account,sshd.root-login",
+                            "--policy=" + policy,
+                            "--max-fail=1");
+
+            assertThat(first.has(ROOT_LOGIN)).as(fixed.out()).isTrue();
+            assertThat(cluster.node(3).has(ROOT_LOGIN)).isFalse();
+            assertThat(inventoryUsesAdmin(cluster)).isTrue();
+            assertThat(loginsDuringTurn).isNotEmpty().containsOnly(false);
+        }
+    }
+
+    private static boolean inventoryUsesAdmin(SimulatedCluster cluster) {
+        try {
+            return Files.readString(cluster.inventory()).contains("ansible_user: admin");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -107,6 +107,10 @@ final class FixApprovalTest {
                 Set.of(CHECK));
         Scan.Result cached = new Scan.Result(scan(after).nodes(), List.of(), List.of(seen), List.of(), Map.of());
 
+        Scan.Result cachedFirst =
+                new Scan.Result(scan("high a").nodes(), List.of(), List.of(seen), List.of(), Map.of());
+
         assertThat(FixApproval.of(baseline("high a"), scan("high a"), cached)).isEqualTo(baseline("high a"));
+        assertThat(FixApproval.of(baseline("high a"), cachedFirst, scan(after))).isEqualTo(baseline("high a"));
     }
 }
