@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Determines whether printed text can be put together from the messages in the program's source. */
 final class ProgramText {
@@ -17,10 +20,13 @@ final class ProgramText {
 
     private static final int RUN = 3;
 
-    private final String source;
+    private final List<String> source;
+    private final Map<String, List<Integer>> positions;
 
     ProgramText(String source) {
-        this.source = " " + String.join(" ", words(source.replace("\\n", " ").replace("%n", " "))) + " ";
+        this.source = words(source.replace("\\n", " ").replace("%n", " "));
+        this.positions =
+                IntStream.range(0, this.source.size()).boxed().collect(Collectors.groupingBy(this.source::get));
     }
 
     /** Returns the phrases with a word that is in no run of three words that the source also has. */
@@ -40,11 +46,17 @@ final class ProgramText {
         int length = Math.min(RUN, words.size());
         int covered = 0;
         for (int start = 0; start <= covered && start + length <= words.size(); start++) {
-            if (source.contains(" " + String.join(" ", words.subList(start, start + length)) + " ")) {
+            if (length > 0 && isInSource(words.subList(start, start + length))) {
                 covered = start + length;
             }
         }
         return covered == words.size();
+    }
+
+    private boolean isInSource(List<String> run) {
+        return positions.getOrDefault(run.getFirst(), List.of()).stream()
+                .anyMatch(start -> source.subList(start, Math.min(source.size(), start + run.size()))
+                        .equals(run));
     }
 
     private static List<String> words(String text) {

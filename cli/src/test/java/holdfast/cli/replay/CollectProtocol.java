@@ -18,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,7 +38,8 @@ record CollectProtocol(String nonce, Map<String, String> keys) {
 
     private static final Pattern REQUIRES = Pattern.compile("(?m)^'?# requires: (.*)");
 
-    private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^\\s'\\\\]++)++");
+    /** By a probe's name and command. Every scan of every replayed node sends nearly the same probes. */
+    private static final Map<List<String>, String> KEYS = new ConcurrentHashMap<>();
 
     /** Empty for any other command, such as a step of a fix. */
     static Optional<CollectProtocol> of(Command command) {
@@ -47,28 +48,47 @@ record CollectProtocol(String nonce, Map<String, String> keys) {
         if (begin < 0) {
             return Optional.empty();
         }
-        List<String> words = new ArrayList<>();
-        Matcher word = WORD.matcher(input).region(begin + BEGIN.length(), input.lastIndexOf("}\ndeadlines() {"));
-        while (word.find()) {
-            words.add(word.group());
-        }
+        List<String> words = words(input.substring(begin + BEGIN.length(), input.lastIndexOf("}\ndeadlines() {")));
         Map<String, String> keys = new LinkedHashMap<>();
         int at = 0;
         // run NAME COMMAND
         for (; at < words.size() && words.get(at).equals("run"); at += 3) {
             String text = words.get(at + 2).replaceFirst("^'before=\\$before_\\d+\nexport before\n", "'");
-            keys.put(words.get(at + 1), key(words.get(at + 1), text));
+            String name = words.get(at + 1);
+            keys.put(name, KEYS.computeIfAbsent(List.of(name, text), _ -> key(name, text)));
         }
         // scripts RUNNER (NAME SECONDS BEFORE BODY -- ARGUMENT... "$N")...
         for (int next = at + 2; next < words.size(); ) {
             int end = next + words.subList(next, words.size()).indexOf("\"$N\"");
             // The policy's logins follow the scope, and matter only if sshd has not loaded its files.
             int last = words.get(next).equals("service.sshd") ? next + 6 : end;
-            String text = library(words.get(next + 3)) + String.join(" ", words.subList(next + 3, last));
-            keys.put(words.get(next), key(words.get(next), text));
+            String name = words.get(next);
+            String body = words.get(next + 3);
+            String text = String.join(" ", words.subList(next + 3, last));
+            keys.put(name, KEYS.computeIfAbsent(List.of(name, text), _ -> key(name, library(body) + text)));
             next = end + 1;
         }
         return Optional.of(new CollectProtocol(input.substring(0, input.indexOf('\n')), keys));
+    }
+
+    /** Splits a script into its words, and keeps their quotes. The probes are long quoted texts, which a pattern reads too slowly. */
+    private static List<String> words(String script) {
+        List<String> words = new ArrayList<>();
+        int start = 0;
+        for (int at = 0; at < script.length(); at++) {
+            char character = script.charAt(at);
+            if (character == '\'') {
+                at = script.indexOf('\'', at + 1);
+            } else if (script.startsWith("\\'", at)) {
+                at++;
+            } else if (character == '\\' || Character.isWhitespace(character)) {
+                if (at > start) {
+                    words.add(script.substring(start, at));
+                }
+                start = at + 1;
+            }
+        }
+        return words;
     }
 
     /** The parts of the library that a probe's body requires. The runner also has those of all other probes. */

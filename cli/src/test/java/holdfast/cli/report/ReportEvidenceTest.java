@@ -167,7 +167,8 @@ final class ReportEvidenceTest {
 
         assertThat(files()).doesNotContainKey("MANIFEST.sig");
         assertThat(files().get("MANIFEST")).contains("verification: FAILED");
-        assertThat(files().get("index.html")).containsSubsequence("failed its verification", "</header>");
+        String page = files().get("index.html");
+        assertThat(page.substring(0, page.indexOf("</header>"))).contains("failed its verification");
     }
 
     @Test

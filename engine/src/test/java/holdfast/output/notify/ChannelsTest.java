@@ -118,6 +118,9 @@ class ChannelsTest {
                 "server",
                 "-keyalg",
                 algorithm,
+                // A longer RSA key takes up to a minute without the optimizing compiler.
+                "-keysize",
+                algorithm.equals("RSA") ? "2048" : "256",
                 "-dname",
                 "CN=localhost",
                 "-ext",

@@ -204,7 +204,7 @@ final class SmtpChannelTest {
         static void start() throws Exception {
             // Exim accesses this directory as its own user.
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-            Path keys = ChannelsTest.keys(directory.resolve("server.p12"), "EC");
+            Path keys = ChannelsTest.keys(directory.resolve("server.p12"), "RSA");
             exim = new Exim(Files.createDirectories(directory.resolve("exim")), keys);
             trust = Optional.of(TlsTrust.with(directory.resolve("exim/cert.pem")));
         }
