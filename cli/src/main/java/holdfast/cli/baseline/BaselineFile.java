@@ -35,7 +35,8 @@ import java.util.Optional;
 public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
 
     private static final String LIMIT =
-            "the limit of %d MiB; give each site a project of its own".formatted(BaselineReader.MAX_LENGTH >> 20);
+            "the limit of %d MiB; give each site a project of its own, with a new baseline file"
+                    .formatted(BaselineReader.MAX_LENGTH >> 20);
 
     /**
      * Reads a file. One without any content counts as missing.
