@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A copy of the program that every user can read, for the tests that start it as a process. Maven runs the tests before it
  * builds the JAR, so the copy is made from the class path. It has a startup cache like the launcher's, which halves the
- * CPU time of most commands. All tests of a JVM share one copy.
+ * CPU time of a short scan. All tests of a JVM share one copy.
  *
  * @param jars the class path
  */

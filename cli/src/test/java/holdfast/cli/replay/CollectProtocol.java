@@ -79,6 +79,9 @@ record CollectProtocol(String nonce, Map<String, String> keys) {
             char character = script.charAt(at);
             if (character == '\'') {
                 at = script.indexOf('\'', at + 1);
+                if (at < 0) {
+                    throw new IllegalArgumentException("the collect script has an unclosed quote");
+                }
             } else if (script.startsWith("\\'", at)) {
                 at++;
             } else if (character == '\\' || Character.isWhitespace(character)) {

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param address the address at which members reach it; empty if unknown
  * @param others the other online members, in ring order starting after this node
  * @param authority the key of the cluster's CA, which distinguishes clusters with the same names; empty if it was not read
- * @param areKnownHosts whether the run's hosts with this CA and the names of the others are certain to be those members
+ * @param areKnownHosts whether each of the others is exactly one host of the inventory
  */
 public record Peers(
         String name, Optional<String> address, List<Peer> others, Optional<String> authority, boolean areKnownHosts) {
