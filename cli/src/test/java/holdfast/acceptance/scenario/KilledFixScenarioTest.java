@@ -166,6 +166,16 @@ final class KilledFixScenarioTest extends Scenario {
         assertThat(scan.with("unknown")).contains(node + " " + check);
         assertThat(scan.message(node, check)).contains(run);
 
+        // A rollback that has begun continues on the node, and may end before another fix reads the lock.
+        Node holder = cluster.nodes().stream()
+                .filter(member -> member.name().equals(node))
+                .findFirst()
+                .orElseThrow();
+        if (holder.has("/var/lib/holdfast/%s/outcome".formatted(directory))) {
+            holder.await("the rollback has released the lock", "! test -e /var/lib/holdfast/lock");
+            return;
+        }
+
         String inventory = holdfast.files().read("project/fleet.yml");
         List<String> runs = runsOnNodes();
         Invocation other = holdfast.run("fix", "--yes", HardeningScenarioTest.HARMLESS_FIXES);
