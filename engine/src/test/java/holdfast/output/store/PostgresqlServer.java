@@ -152,7 +152,8 @@ final class PostgresqlServer implements AutoCloseable {
     public void close() throws IOException {
         process.getOutputStream().close();
         try {
-            if (!process.waitFor(30, TimeUnit.SECONDS)) {
+            // This includes the deletion of several hundred files for each database.
+            if (!process.waitFor(3, TimeUnit.MINUTES)) {
                 throw new IOException("PostgreSQL did not stop; its directory is " + directory);
             }
         } catch (InterruptedException e) {
