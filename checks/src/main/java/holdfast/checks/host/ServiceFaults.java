@@ -27,10 +27,15 @@ import java.util.Optional;
  */
 record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
     /**
-     * Enabling the unit would restore its alias sshd.service, and systemd 257 treats a running service as stopped when
-     * it gains an alias.
+     * The services with an alias, such as sshd.service, and the target that starts each. Enabling would restore the
+     * alias, and systemd 257 can treat a running service as stopped when it gains one.
      */
-    private static final String ENABLE_SSH = "systemctl add-wants -q multi-user.target ssh.service";
+    private static final Map<String, String> ALIASED = Map.ofEntries(
+            Map.entry(BootUnits.SSH, "multi-user.target"),
+            Map.entry("pve-guests.service", "multi-user.target"),
+            Map.entry("chrony.service", "multi-user.target"),
+            Map.entry("ntpsec.service", "multi-user.target"),
+            Map.entry("systemd-timesyncd.service", "sysinit.target"));
 
     /** A fault, and the services that it keeps from starting. */
     record Found(BootFault fault, List<String> services, boolean isCertain) {}
@@ -114,12 +119,15 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
     }
 
     private static BootFault disabled(String name) {
+        String enable = ALIASED.containsKey(name)
+                ? "systemctl add-wants -q %s %s".formatted(ALIASED.get(name), name)
+                : "systemctl enable -q " + name;
         return new BootFault(
                 BootFaultKind.SERVICE_DISABLED.id(name),
                 "%s is running but disabled, so it will not start at the next boot".formatted(name),
                 Severity.HIGH,
                 Remedy.steps(new Change.Run(
-                                name.equals(BootUnits.SSH) ? ENABLE_SSH : "systemctl enable -q " + name,
+                                enable,
                                 "enable %s at boot".formatted(name),
                                 "systemctl disable -q " + name,
                                 List.of(),

@@ -28,7 +28,7 @@ final class ServiceFaultsTest {
         corosync-program    | false | /usr/local/sbin/wait-for-vpn     | corosync.service.d/local.conf
         cycle               | false | after corosync.service           | pve-cluster.service.d/local.conf
         cycle-by-other-unit | false | ordering cycle                   | /etc/systemd/system/offload.service
-        chrony-disabled     | true  | running but disabled             | systemctl enable -q chrony.service
+        chrony-disabled     | true  | running but disabled             | systemctl add-wants -q multi-user.target chrony.service
         networking-disabled | false | running but disabled             | systemctl enable -q networking.service
         cluster-masked      | false | pve-cluster.service is masked    | systemctl unmask pve-cluster.service
         required-missing    | false | wg-quick@wg0.service             | corosync.service.d/local.conf

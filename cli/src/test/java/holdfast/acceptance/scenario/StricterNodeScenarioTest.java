@@ -125,6 +125,7 @@ final class StricterNodeScenarioTest extends Scenario {
         node.sh("systemctl disable -q rsyslog");
         assertThat(fix(FORWARDING)).contains("fix --reconcile");
         assertThat(node.succeeds("systemctl is-enabled rsyslog")).isTrue();
+        assertThat(node.sh("pgrep -x rsyslogd").lines()).hasSize(1);
 
         holdfast.usePolicy(policy.formatted(collector.clusterAddress(), 514, "transport: tcp"));
         holdfast.expect(1, "fix", "--yes", "-l", node.name(), "--checks=" + FORWARDING);

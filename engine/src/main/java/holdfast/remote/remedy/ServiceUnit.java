@@ -46,8 +46,7 @@ public record ServiceUnit(String id, String load, String active, String unitFile
             commands.add("systemctl unmask -q" + runtime() + " " + id);
             words.add("unmask");
         }
-        // Static and indirectly started units cannot be enabled.
-        if (unitFile.equals("disabled") || (isMasked() && !linked)) {
+        if (needsEnabling()) {
             commands.add("systemctl enable -q " + id);
             words.add("enable");
         }
@@ -62,16 +61,23 @@ public record ServiceUnit(String id, String load, String active, String unitFile
                         + "systemctl enable --now " + name());
     }
 
+    /** Static and indirectly started units cannot be enabled. */
+    private boolean needsEnabling() {
+        return unitFile.equals("disabled") || (isMasked() && !linked);
+    }
+
     /** Like {@link #start}, but a running service is restarted, also by the undo. */
     public Change.Run restart(Duration limit) {
         Change.Run start = start(limit);
+        // If enabling adds an alias, systemd can lose track of the running process, and would start a second one.
+        String stop = isActive() && needsEnabling() ? "systemctl stop %s && ".formatted(name()) : "";
         return new Change.Run(
-                        start.command().replace("systemctl start ", "systemctl restart "),
+                        stop + start.command().replace("systemctl start ", "systemctl restart "),
                         isActive() ? start.purpose().replace("start ", "restart ") : start.purpose(),
                         restore().replace("systemctl start ", "systemctl restart "),
                         List.of(),
                         limit,
-                        start.manual().replace("enable --now ", "enable ") + " && systemctl restart " + name())
+                        stop + start.manual().replace("enable --now ", "enable ") + " && systemctl restart " + name())
                 .declaring(start.effects())
                 .loading(Service.restartOf(id));
     }

@@ -56,6 +56,20 @@ final class ServiceUnitTest {
     }
 
     @Test
+    void runningServiceIsStoppedOnlyIfItMustBeEnabled() {
+        Duration limit = Duration.ofSeconds(9);
+        Change.Run enabling = found("active", "disabled", false).restart(limit);
+
+        assertThat(enabling.command())
+                .isEqualTo(
+                        "systemctl stop ntpsec && systemctl enable -q ntpsec.service && systemctl restart ntpsec.service");
+        assertThat(enabling.manual())
+                .isEqualTo("systemctl stop ntpsec && systemctl enable ntpsec && systemctl restart ntpsec");
+        assertThat(found("active", "enabled", true).restart(limit).command())
+                .isEqualTo("systemctl restart ntpsec.service");
+    }
+
+    @Test
     void activatingOrDeactivatingUnitIsChanging() {
         assertThat(found("activating", "enabled", true).isChanging()).isTrue();
         assertThat(found("deactivating", "enabled", true).isChanging()).isTrue();

@@ -153,7 +153,7 @@
       - any: [{unit: rsyslog.service, active: true}, {unit: rsyslog.service, enabled: true}]
   require:
     - {unit: rsyslog.service, active: true, enabled: true}
-  advice: systemctl enable --now rsyslog
+  advice: systemctl stop rsyslog && systemctl enable --now rsyslog
 
 - id: cis.rsyslog-input
   title: The journal forwards to rsyslog

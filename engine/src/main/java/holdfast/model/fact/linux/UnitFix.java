@@ -115,6 +115,13 @@ final class UnitFix {
                     id + " has connected clients",
                     "move the clients to another server, or waive the check for this node"));
         }
+        if (does("enable") && unit.activeState().equals(UnitFact.ACTIVE)) {
+            steps = steps.given(new Change.Precondition(
+                    start + "can_enable_running " + Shell.quote(id),
+                    "systemd could lose track of the running %s when its alias is added".formatted(id),
+                    "enable it while it is stopped: systemctl stop %1$s && systemctl enable --now %1$s"
+                            .formatted(Shell.word(id))));
+        }
         List<String> stopped = affected(does("stop") ? "stops" : "")
                 .filter(row -> row.state().equals(UnitFact.ACTIVE))
                 .map(Affected::name)

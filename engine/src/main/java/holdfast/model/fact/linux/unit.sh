@@ -27,6 +27,13 @@ start() {
     sync "$kept/stop" && systemctl start "$1"
 }
 
+# If another unit refers to a new alias, the reload can give the running unit the stopped state of that name (systemd 257).
+can_enable_running() {
+    for name in $(systemctl cat "$1" | sed -n 's/^Alias=//p'); do
+        if systemctl list-units --all --state=not-found --plain --no-legend "$name" | grep -q .; then return 1; fi
+    done
+}
+
 restore() {
     [ -e "$kept/before" ] || return 0
     [ -s "$kept/after" ] || links >"$kept/after"
